@@ -6,18 +6,20 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { dependencyFolderNames, isPythonEnvironment } from '../paths/dependency-folders.ts';
 
 export type MachineFileKind = 'dependencies' | 'cache' | 'system';
 
 /** Returns null for an entry that may be the user's. Only the entry at the absolute `path` counts, not the folders above it. */
 export function machineFileKindOf(path: string, isFolder: boolean): MachineFileKind | null {
   const name = basename(path);
-  // These two are often links.
-  if (name === 'node_modules' || name === '.venv') return 'dependencies';
+  // These are often links.
+  if (dependencyFolderNames.has(name)) return 'dependencies';
   if (!isFolder) return isSystemFile(name) ? 'system' : null;
 
-  const contains = (marker: string): boolean => existsSync(toFsPath(join(path, marker)));
-  if (contains('pyvenv.cfg') || contains('conda-meta')) return 'dependencies';
+  if (isPythonEnvironment(path)) return 'dependencies';
   // Cargo tags `target` too, which holds the program that the user wants.
-  return name === '__pycache__' || (name.startsWith('.') && contains('CACHEDIR.TAG')) ? 'cache' : null;
+  return name === '__pycache__' || (name.startsWith('.') && existsSync(toFsPath(join(path, 'CACHEDIR.TAG'))))
+    ? 'cache'
+    : null;
 }

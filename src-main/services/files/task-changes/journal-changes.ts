@@ -1,4 +1,5 @@
 /** Translates a view's journal into the names of a result list, and finds what the scan of the task's folder cannot tell. */
+import { posix } from 'node:path';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import {
   isOutsideName,
@@ -7,12 +8,14 @@ import {
   type ReportedChanges,
 } from '../../../formats/view-changes.ts';
 import type { GivenVersion, ViewChange } from '../../../ports/view-journal.ts';
+import { dependencyFolderNames } from '../paths/dependency-folders.ts';
 import { parentsOf, renamedPath } from '../paths/relative-paths.ts';
 
 type Original = { -readonly [Key in keyof ChangedOriginal]: ChangedOriginal[Key] };
 
 /** The folders that may turn out to be a repository's, dependencies or a cache. Only the submitter can tell. */
-const toolFolderName = /(^|\/)(\.[^/]+|node_modules|__pycache__)$/;
+const isToolFolderName = (name: string): boolean =>
+  /^\.[^/]|^__pycache__$/.test(name) || dependencyFolderNames.has(name);
 
 export class JournalChanges {
   /** By name, whether each new entry is a folder. */
@@ -50,7 +53,7 @@ export class JournalChanges {
   /** Whether a name lies in a hidden folder, dependencies or bytecode that existed before the task, and was not sent. */
   isInToolFolder(name: string): boolean {
     const isToolFolder = (folder: string): boolean =>
-      toolFolderName.test(folder) && !this.created.has(folder) && !this.#sent.has(folder);
+      isToolFolderName(posix.basename(folder)) && !this.created.has(folder) && !this.#sent.has(folder);
     return parentsOf([name]).values().some(isToolFolder);
   }
 

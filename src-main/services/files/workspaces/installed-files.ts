@@ -11,13 +11,16 @@ import { isBirthTimeFaked } from '../../../os/birth-time.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import type { TreeReader } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
+import { dependencyFolderNames, isPythonEnvironment } from '../paths/dependency-folders.ts';
 import { createFolderInside } from '../task-folders/paths-inside.ts';
 import { scanTree } from './scan-tree.ts';
 
 /** Whether a folder holds installed packages. Commands write only caches there, never results. */
-export const isPackageFolder = (root: string, path: string): boolean =>
-  /(^|\/)(node_modules|\.?venv)$/.test(path) ||
-  ['pyvenv.cfg', 'conda-meta'].some((name) => existsSync(join(root, path, name)));
+export function isPackageFolder(root: string, path: string): boolean {
+  const name = posix.basename(path);
+  // Among what a set-up has created, the name `venv` is enough.
+  return dependencyFolderNames.has(name) || name === 'venv' || isPythonEnvironment(join(root, path));
+}
 
 /** Package folders, hidden paths and folders with a `CACHEDIR.TAG` are assumed to hold no results. */
 const isCache = (root: string, path: string): boolean =>

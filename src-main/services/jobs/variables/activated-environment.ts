@@ -6,6 +6,7 @@ import { delimiter, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { CheckedSubmission, Surroundings } from '../../../../shared/contract/submission.ts';
 import { isToolFolder } from '../../common/tool-folders.ts';
 import { containsHome } from '../../files/paths/contains-home.ts';
+import { isPythonEnvironment } from '../../files/paths/dependency-folders.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -58,9 +59,6 @@ export async function findProgramOfLocalEnvironment(
   }
   return undefined;
 }
-
-export const isPythonEnvironment = (folder: string): boolean =>
-  ['pyvenv.cfg', 'conda-meta'].some((marker) => existsSync(join(folder, marker)));
 
 export const isPath = (program: string): boolean => /[\\/]/.test(program);
 

@@ -11,7 +11,8 @@ import { nullIfOutOfReach, withReadFailure } from '../../common/file-failure.ts'
 import { isToolFolder } from '../../common/tool-folders.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { realFolder } from '../../files/paths/real-path.ts';
-import { isPath, isPythonEnvironment, locate, searchPathOf } from './activated-environment.ts';
+import { isPythonEnvironment } from '../../files/paths/dependency-folders.ts';
+import { isPath, locate, searchPathOf } from './activated-environment.ts';
 import type { Mentions } from './inherited-variables.ts';
 import { textOf } from './names-in-files.ts';
 

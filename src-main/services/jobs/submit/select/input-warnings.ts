@@ -7,9 +7,10 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { rulesWithoutGit } from '../../../files/inputs/git-rules.ts';
+import { dependencyFolderNames } from '../../../files/paths/dependency-folders.ts';
 
 /** Folders that tools manage, and that are rarely meant to be sent whatever their size. */
-const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
+const toolFolders = new Set(['.git', '.hg', '.svn', '.tox', '.terraform', ...dependencyFolderNames]);
 /** Folders that are often generated. Like those that git ignores, they are reported only when large. */
 const buildFolders = new Set(['target', 'venv', '.gradle', '.cache', '.next', '__pycache__']);
 const largeFolder = { bytes: 1_024 ** 2, files: 200 };

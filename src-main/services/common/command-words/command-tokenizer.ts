@@ -72,38 +72,63 @@ function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
   return [...words.slice(0, script.from), ...inner, ...words.slice(script.to)];
 }
 
-/** Splits a shell script into words. Comments and here-documents are dropped. */
+/** Splits a shell script into words, including those of command substitutions and nested scripts. */
 export function tokenizeScript(script: string, shell: Shell): readonly CommandWord[] {
   if (/^\{[^{}]*\}$/.test(script) && !/[;\n]/.test(script)) return [{ text: script, role: 'script', shell }];
-  const found: CommandWord[] = [];
-  let command: CommandWord[] = [];
-  const targets: CommandWord[] = [];
+  return splitScript(script, shell).flatMap(({ substitutions, words, targets }) => [
+    ...substitutions.flatMap((inner) => tokenizeScript(inner, shell)),
+    ...withScripts(words),
+    ...targets,
+  ]);
+}
+
+/** What stands between two separators of a script. */
+export interface SimpleCommand {
+  /** The separator before the command; empty at the start of the script. */
+  readonly after: string;
+  /** Includes the files after `<`. */
+  readonly words: CommandWord[];
+  /** The words without redirections and line continuations. */
+  readonly argv: string[];
+  /** The files after `>` and `>>`. */
+  readonly targets: CommandWord[];
+  /** The scripts of the command substitutions in `words`. */
+  readonly substitutions: string[];
+}
+
+const newCommand = (after: string): SimpleCommand => ({ after, words: [], argv: [], targets: [], substitutions: [] });
+
+/** Splits a shell script into simple commands. Comments and here-documents are dropped. */
+export function splitScript(script: string, shell: Shell): readonly SimpleCommand[] {
+  let command = newCommand('');
+  const commands = [command];
   let previous: Partial<Record<string, string>> = {};
   for (const { groups = {} } of `${script.replace(hereDocument, '$3')}\n`.matchAll(tokens[shell])) {
     const { word, separator } = groups;
     if (separator !== undefined) {
-      found.push(...withScripts(command), ...targets.splice(0));
-      command = [];
+      command = newCommand(separator);
+      commands.push(command);
     } else if (word !== undefined && previous['output'] !== undefined) {
       const redirection = previous['output'];
       const role = redirection.endsWith('>>') ? 'appended' : 'written';
       // After `>&` comes a file descriptor.
-      if (!redirection.endsWith('&')) targets.push({ text: unquoted(word, shell), role });
+      if (!redirection.endsWith('&')) command.targets.push({ text: unquoted(word, shell), role });
     } else if (word !== undefined && previous['text'] === undefined) {
       // The slash tells the home folder from a quoted tilde.
       const text = word === '~' ? '~/' : unquoted(word, shell);
-      const hasProgram = command.some(({ role }) => role === 'program');
-      const isProgram = !hasProgram && previous['input'] === undefined && !isBeforeProgram(word);
+      const isInput = previous['input'] !== undefined;
+      const hasProgram = command.words.some(({ role }) => role === 'program');
+      const isProgram = !hasProgram && !isInput && !isBeforeProgram(word);
       const isGlob = /[*?]/.test(word.replace(quoted[shell], ''));
       const argumentRole = isGlob ? 'glob' : 'argument';
-      command.push({ text, role: isProgram ? 'program' : argumentRole });
-      // The word may contain command substitutions.
+      command.words.push({ text, role: isProgram ? 'program' : argumentRole });
+      if (!isInput && word !== '\\\n') command.argv.push(text);
       for (const [, inner, inBackticks = ''] of word.matchAll(/\$\(([^()]*)\)|`([^`]*)`/g))
-        found.push(...tokenizeScript(inner ?? inBackticks, shell));
+        command.substitutions.push(inner ?? inBackticks);
     }
     previous = groups;
   }
-  return found;
+  return commands;
 }
 
 const unquoted = (word: string, shell: Shell): string =>

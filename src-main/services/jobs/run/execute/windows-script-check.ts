@@ -9,6 +9,7 @@ import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { splitScript, type SimpleCommand } from '../../../common/command-words/command-tokenizer.ts';
 import { simpleWrappers } from '../../../common/command-words/wrapper-programs.ts';
 import { isPosixShell, shellOperand, shellScriptsIn } from '../../../common/shell-scripts.ts';
 
@@ -32,13 +33,15 @@ export async function windowsScriptFailure(
 ): Promise<Failure | null> {
   if (platform === 'win32') return null;
   const inlineCommands = shellScriptsIn(argv).flatMap(({ language, from }) =>
-    language === 'posix' ? simpleCommands(argv[from] ?? '') : [],
+    language === 'posix' ? splitScript(argv[from] ?? '', 'posix') : [],
   );
-  const scripts = [argv, ...inlineCommands].flatMap((command) => scriptOf(command) ?? []).filter(isInTaskFolder);
+  const scripts = [argv, ...withoutParenthesised(inlineCommands)]
+    .flatMap((command) => scriptOf(command) ?? [])
+    .filter(isInTaskFolder);
   for (const script of scripts.slice(0, scriptsMax)) {
     // A task may convert its script first, as in `dos2unix a.sh && ./a.sh`.
     const name = script.path.replace(/^\.\//, '');
-    const mayBeConverted = inlineCommands.some((command) => command.includes(name) && scriptOf(command) === null);
+    const mayBeConverted = inlineCommands.some((command) => mentions(command, name) && scriptOf(command.argv) === null);
     if (mayBeConverted) continue;
     const message = problemOf(script, await readHead(join(folder, script.path)));
     if (message !== null) return makeFailure('bad-input', message);
@@ -47,14 +50,16 @@ export async function windowsScriptFailure(
 }
 
 /**
- * Splits a script into simple commands, approximately. Quoted text is left out; a script that is missed only loses the
- * clear error message.
+ * The arguments of each command, unless it touches a parenthesis. There, a path may be an element of an array or a pattern of
+ * `case`, and a task must not be refused for it.
  */
-const simpleCommands = (script: string): readonly (readonly string[])[] =>
-  script
-    .replace(/'[^']*'|"[^"]*"/g, '_')
-    .split(/[;&|\n]/)
-    .map((command) => command.trim().split(/\s+/));
+const withoutParenthesised = (commands: readonly SimpleCommand[]): readonly (readonly string[])[] =>
+  commands
+    .filter(({ after, argv }, at) => !/[()]/.test(after) && (argv.length > 1 || commands[at + 1]?.after !== ')'))
+    .map(({ argv }) => argv);
+
+const mentions = ({ words, targets }: SimpleCommand, name: string): boolean =>
+  [...words, ...targets].some(({ text }) => text === name);
 
 /** The script file that a simple command runs; null if it runs none. */
 function scriptOf(argv: readonly string[]): Script | null {

@@ -21,6 +21,7 @@ it.each<[string, Partial<CommandPaths>]>([
   ['cd sub; echo 1 >> a', { appended: ['a', 'sub/a'] }],
   ['echo 1 >> $PWD/a', { appended: ['a'] }],
   ['mkdir -p out logs', { created: ['out', 'logs'] }],
+  ['mkdir out \\', { created: ['out'] }],
 ])('reads %s', (script, paths) => {
   expect(read(script)).toMatchObject(paths);
 });

@@ -78,7 +78,7 @@ it('every link between the documents resolves', async () => {
 
 it('every command in the documents is a valid skein command', async () => {
   const wrong: string[] = [];
-  for (const page of pages.filter((each) => each !== 'CHANGELOG.md')) {
+  for (const page of pages.filter((each) => !['CHANGELOG.md', 'docs/earlier-releases.md'].includes(each))) {
     for (const line of commandsIn(await textOf(page))) {
       const complaint = await findUsageError(line);
       if (complaint !== '') wrong.push(`${page}: ${line}: ${complaint}`);

@@ -11,7 +11,8 @@ const pages = [
   'README.md',
   ...['docs', 'docs/reference'].flatMap((folder) =>
     readdirSync(join(root, folder))
-      .filter((name) => name.endsWith('.md'))
+      // Like the changelog, which it continues, that page has steps for old installations and no examples.
+      .filter((name) => name.endsWith('.md') && name !== 'earlier-releases.md')
       .map((name) => `${folder}/${name}`),
   ),
 ]

@@ -21,7 +21,7 @@ export function addRunCommand(program: Command, run: ActionFactory): void {
     program
       .command('run')
       .description(
-        'run a command on one of the swarm’s machines, show its output and exit with its exit code. Files that the command names are sent along, and files that it creates are copied back',
+        'run a command on one of the swarm’s machines, show its output and exit with its exit code. It gets the files that it needs, and what it creates, edits or deletes is changed in your folder',
       )
       .summary('run a command on one machine and show its output'),
     ['matrix', 'batch'],

@@ -12,7 +12,7 @@ import { InputReadProgress } from '../services/jobs/submit/store/input-read-prog
 import { submitJob } from '../services/jobs/submit/submit-job.ts';
 import { jobView } from '../services/jobs/views/jobs-view.ts';
 import { awaitedMachines } from '../services/plans/awaited-machines.ts';
-import { PlanScheduler } from '../services/plans/plan-scheduler.ts';
+import { Plans } from '../services/plans/plans.ts';
 import { PlanStore } from '../services/plans/plan-store.ts';
 import { withoutRemovedMachines } from '../services/plans/removed-machines.ts';
 import type { AutomationParts, FileParts, RunningPeer } from '../services/running-peer.ts';
@@ -35,7 +35,7 @@ export async function openAutomationParts(
     home: jobUploadsOf(home),
     scheduledFolders: () => planStore.list().map(({ submission }) => submission.cwd),
   });
-  const plans = new PlanScheduler({
+  const plans = new Plans({
     self,
     replica,
     membership,

@@ -58,7 +58,7 @@ import type { LoadQueries } from './load/load-queries.ts';
 import type { ExclusiveLocks } from './locks/exclusive-locks.ts';
 import type { LockDelayReleaser } from './locks/lock-delay-releaser.ts';
 import type { Mail } from './mail/mail.ts';
-import type { PlanScheduler } from './plans/plan-scheduler.ts';
+import type { Plans } from './plans/plans.ts';
 import type { LargeMessageBodies } from './queues/large-bodies.ts';
 import type { QuorumRecovery } from './recovery/quorum-recovery.ts';
 import type { AttributePublisher } from './replica/attribute-publisher.ts';
@@ -214,7 +214,7 @@ export interface MessagingParts {
 /** Jobs that no command line waits for, and what follows a job. */
 export interface AutomationParts {
   /** This machine's schedules and workflows. */
-  readonly plans: PlanScheduler;
+  readonly plans: Plans;
   readonly hooks: JobHooks;
   /** Files uploaded by a browser UI, which cannot supply paths; `jobUploads` holds those used as job inputs. */
   readonly browserUploads: BrowserUploads;

@@ -22,7 +22,7 @@ import { similarScheduleWarnings } from './duplicate-schedules.ts';
 import { watchRoot, type WatchPeer } from './folder-feed.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
 import { skippedByWatch } from './plan-notices.ts';
-import type { PlanScheduler } from './plan-scheduler.ts';
+import type { Plans } from './plans.ts';
 import type { NewPlan } from './plan-times.ts';
 import { dependenciesOf, jobNameOf, resolveStepDependencies } from './step-dependencies.ts';
 import { checkStepInputs } from './step-handover.ts';
@@ -42,7 +42,7 @@ export interface PlansServiceOptions {
 export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 'runTool'> {
   readonly self: NodeId;
   readonly membership: MembershipSet;
-  readonly plans: PlanScheduler;
+  readonly plans: Plans;
   readonly answers: Pick<RememberedAnswers, 'add'>;
 }
 

@@ -9,7 +9,7 @@ import { contentHash, sessionId, type JobId } from '../../../../shared/domain/id
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { AllUpToDateError } from '../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import { PlanStore } from '../../../../src-main/services/plans/plan-store.ts';
-import { PlanScheduler } from '../../../../src-main/services/plans/plan-scheduler.ts';
+import { Plans } from '../../../../src-main/services/plans/plans.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from '../fakes.ts';
 
 export const submission = submissionSchema.parse({ argv: ['true'], cwd: '/tmp', name: 'backup' });
@@ -18,7 +18,7 @@ export const nightly = { type: 'every', text: 'day at 02:00', timeZone: 'Europe/
 export let home: string;
 export let clock: ManualClock;
 export let replica: LocalReplica;
-export let plans: PlanScheduler;
+export let plans: Plans;
 let refusal: Failure | FailureError | null;
 let lists = 0;
 export let submitted: Submission[];
@@ -42,7 +42,7 @@ const awaited = (job: JobId) => (arriving.has(job) ? [replica.state().tasks.task
 
 /** Creates and starts the scheduler, as a node does at start-up. */
 export async function start(): Promise<void> {
-  plans = new PlanScheduler({
+  plans = new Plans({
     taskFiles: {
       readList: () => expect.unreachable('no step hands on results'),
       release: () => expect.unreachable('nothing is held'),
@@ -107,7 +107,7 @@ export function useScheduler(): void {
   });
 }
 
-export const add = async (more: Partial<Parameters<PlanScheduler['add']>[0]> = {}): Promise<Plan> =>
+export const add = async (more: Partial<Parameters<Plans['add']>[0]> = {}): Promise<Plan> =>
   english(await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
 
 /**

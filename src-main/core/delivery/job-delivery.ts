@@ -33,7 +33,7 @@ const retryBackoff = { firstMs: 1_000, longestMs: 60_000 };
 /**
  * The state machine that takes each result of one job from the end of its task into the results folder, and holds the
  * job (starts no more tasks) while results cannot be written. It does no I/O: `step` takes an input and returns
- * effects, which `services/files/results/result-delivery.ts` carries out. `Reason` is an error for the user, which is
+ * effects, which `services/files/results/delivery-loop.ts` carries out. `Reason` is an error for the user, which is
  * only passed on. See "Delivery" in docs/protocols/files.md.
  */
 export class JobDelivery<Reason> {

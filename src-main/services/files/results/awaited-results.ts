@@ -32,7 +32,7 @@ export interface AwaitedResultsOptions {
 /** Whether a task runs again if its results are lost with their machine. Otherwise it fails. */
 export const rerunsLostResults = (spec: JobSpec): boolean => traitsOf(spec).mayRepeat && spec.messages === undefined;
 
-/** The parts of `ResultDelivery` that are needed here. */
+/** The parts of `DeliveryLoop` that are needed here. */
 interface Delivery {
   readonly jobs: ReadonlyMap<JobId, OwnJob>;
   readonly stopping: AbortSignal;

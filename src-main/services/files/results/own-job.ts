@@ -1,4 +1,4 @@
-/** The per-job state that `result-delivery.ts`, `delivery-io.ts` and `delivery-view.ts` share. */
+/** The per-job state that `result-delivery.ts`, `delivery-loop.ts`, `delivery-io.ts` and `delivery-view.ts` share. */
 import type { Text } from '../../../../shared/language/message.ts';
 import type { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { ResultLocation } from '../../../core/delivery/messages.ts';

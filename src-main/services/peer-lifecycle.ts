@@ -15,36 +15,25 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { sentences, type Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
-import type { Departure } from '../core/membership/voter-selection-input.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { StoredRecord } from '../store/record.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { WordComparison } from '../swarm/pairing-protocol.ts';
-import type { ChangeNotifier } from './common/live-view.ts';
 import { resolveMember } from './common/name-resolution.ts';
 import { selfRemoved } from './common/member-removal.ts';
-import { unlessAborted } from './common/concurrency.ts';
-import { succeeds } from './common/succeeds.ts';
-import { handOverCopies } from './jobs/handover.ts';
-import { handOverVote } from './consensus/voter-handover.ts';
 import { requirePeer, type PeerHolder } from './common/peer-holder.ts';
 import type { RunningPeer } from './running-peer.ts';
 import type { InviteParameters, MembershipControl } from './swarm/swarm-service.ts';
-import type { DepartureCleanup } from './swarm/departure-cleanup.ts';
-import { lastArchivedMembership, archiveMembership } from './swarm/membership-archive.ts';
+import { closeMembership, type CloseMembershipOptions } from './swarm/close-membership.ts';
+import { MachineName, type MachineNameOptions } from './swarm/machine-name.ts';
+import {
+  announceShutdown,
+  announceSleep,
+  announceWaking,
+  departForGood,
+  type DepartureOptions,
+} from './swarm/peer-departure.ts';
+import { lastArchivedMembership } from './swarm/membership-archive.ts';
 import type { SwarmHome } from './common/home-paths.ts';
-import { detachPlans } from './plans/detach-plans.ts';
 import { unfinishedJobs } from './swarm/start-over.ts';
-
-/** How long a voter that leaves permanently waits for the others to choose a configuration without it. */
-const leaveHandoverMs = 8_000;
-
-/**
- * The handover wait when a voter only stops or sleeps. It is short because the others can wait for its return, and its
- * user should not have to wait.
- */
-const stopHandoverMs = 1_500;
 
 export interface PeerOpening {
   readonly membership: MembershipSet;
@@ -73,34 +62,15 @@ interface JoinSteps {
   readonly enter: (granted: GrantedMembership) => Promise<Result<null>>;
 }
 
-export interface PeerLifecycleOptions {
-  readonly self: NodeId;
-  /** The name that the node was started with, which replaces the one from an earlier swarm. */
-  readonly name: string | undefined;
-  readonly chosenName: Pick<
-    StoredRecord<{ name: string; startedAs?: string | undefined }>,
-    'read' | 'write' | 'remove'
-  >;
-  readonly home: SwarmHome;
-  readonly logger: Logger;
-  readonly clock: Clock;
-  readonly changes: ChangeNotifier;
-  openMembership(folder: string): Promise<Result<MembershipSet | null>>;
+export interface PeerLifecycleOptions
+  extends MachineNameOptions, DepartureOptions, CloseMembershipOptions<RunningPeer> {
   saveMembership(membership: MembershipSet): Promise<Result<void>>;
   foundMembership(name: string): Result<MembershipSet>;
   join(link: string, steps: JoinSteps): Promise<Result<GrantedMembership>>;
   rememberAddresses(addresses: readonly string[]): Promise<void>;
   open(opening: PeerOpening): Promise<OpenedPeer>;
-  revoke(membership: MembershipSet, member: NodeId, reason: Text): Result<null>;
   invite(opened: OpenedPeer, request: InviteParameters): Promise<Result<Invitation>>;
   closeInvitations(): Promise<void>;
-  /** Called when the files of a past membership have been moved aside. */
-  onArchived(): Promise<void>;
-  readonly cleanup: DepartureCleanup;
-  /** Saves the files that would otherwise be lost with the membership. `peer` has stopped, and is null if none ran. */
-  saveUndelivered(membership: MembershipSet, peer: RunningPeer | null): Promise<void>;
-  /** See `PolicyFile.bindTo`. */
-  bindPermissions(swarm: string | null, wasMember?: boolean): Promise<void>;
 }
 
 interface ArchiveOptions {
@@ -114,6 +84,7 @@ interface ArchiveOptions {
 export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl {
   readonly self: NodeId;
   readonly #options: PeerLifecycleOptions;
+  readonly #name: MachineName;
   #opened: OpenedPeer | null = null;
   #replaced = new AbortController();
   /** Founding, joining and leaving are mutually exclusive. */
@@ -124,27 +95,20 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   /** Set when a restart failed half-way: the peer still shows its last state, but all its components have stopped. */
   #ended = false;
   #removal: Failure | null = null;
-  #name: string | undefined;
 
   constructor(options: PeerLifecycleOptions) {
     this.self = options.self;
     this.#options = options;
-    this.#name = options.name;
+    this.#name = new MachineName(options);
   }
 
   /** This machine's name in its swarm, or the one that it takes into the next. Undefined if it has never had one. */
   get name(): string | undefined {
-    return this.#nameIn(this.current?.membership) ?? this.#name;
+    return this.#name.get(this.current?.membership);
   }
 
-  async nameSelf(name: string): Promise<void> {
-    this.#name = name;
-    this.#options.changes.changed();
-    await this.#options.chosenName.write({ name, startedAs: this.#options.name });
-  }
-
-  #nameIn(membership: MembershipSet | undefined): string | undefined {
-    return (membership?.member(this.self) ?? membership?.formerMember(this.self))?.name;
+  nameSelf(name: string): Promise<void> {
+    return this.#name.choose(name);
   }
 
   get current(): RunningPeer | null {
@@ -173,15 +137,14 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   async #loadLastMembership(): Promise<void> {
     await this.#completeDeparture();
-    const chosen = await this.#options.chosenName.read();
-    if (chosen !== null && [undefined, chosen.startedAs].includes(this.#options.name)) this.#name = chosen.name;
+    await this.#name.loadChosen();
     const folder = await lastArchivedMembership(this.#options.home);
     // A journal is left if the membership file was moved aside by hand.
     await this.#options.bindPermissions(null, folder !== null || existsSync(this.#options.home.journal));
     const last = folder === null ? null : await this.#options.openMembership(folder);
     if (last?.ok !== true || last.value === null) return;
     this.#removal = selfRemoved(last.value, this.self);
-    this.#name ??= this.#nameIn(last.value);
+    this.#name.fallBackTo(last.value);
   }
 
   /** Goes on with a departure that a crash has interrupted. The node starts even if that fails. */
@@ -197,16 +160,15 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   /** Notifies the swarm immediately that this machine is about to sleep or has woken up. Resolves when it may sleep. */
   async reportSleep(aboutToSleep: boolean): Promise<void> {
     const peer = this.current;
-    peer?.hints.announceAbsence(aboutToSleep ? 'asleep' : null);
-    peer?.announceDeparture(aboutToSleep ? 'suspend' : null);
-    if (aboutToSleep && peer !== null) await this.#handOver(peer, 'suspend', stopHandoverMs);
+    if (peer === null) return;
+    if (aboutToSleep) await announceSleep(this.#options, peer);
+    else announceWaking(peer);
   }
 
   async stop(): Promise<void> {
     await this.#removing;
     await this.#options.closeInvitations();
-    this.current?.hints.announceAbsence('off');
-    if (this.current !== null) await this.#handOver(this.current, 'shutdown', stopHandoverMs);
+    if (this.current !== null) await announceShutdown(this.#options, this.current);
     await this.#close();
   }
 
@@ -297,7 +259,10 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     const peer = this.current;
     if (peer === null) return;
     await this.#options.closeInvitations();
-    if (peer.membership.members().length > 1) await this.#depart(peer);
+    if (peer.membership.members().length > 1) {
+      this.#stopWatching?.();
+      await departForGood(this.#options, peer);
+    }
     await this.#archive(options);
   }
 
@@ -319,40 +284,6 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     return found.ok ? this.#options.revoke(peer.membership, found.value, reason) : found;
   }
 
-  /** Leaves gracefully while still a member: stops work, ends the session and hands over the voter seat. */
-  async #depart(peer: RunningPeer): Promise<void> {
-    this.#stopWatching?.();
-    // At once, so that this machine does not become a voter again while its tasks stop.
-    peer.announceDeparture('leave');
-    await peer.executor.stop();
-    // Tasks may have ended since the check before leaving.
-    await succeeds(peer.outputHandover.passOn(AbortSignal.timeout(leaveHandoverMs)));
-    await peer.sessionManager.stop();
-    // Hand over before signing the departure: after that the others ignore this machine, including its votes.
-    await this.#handOver(peer, 'leave', leaveHandoverMs);
-    const revoked = this.#options.revoke(peer.membership, this.self, msg('node.leftSwarm'));
-    if (!revoked.ok)
-      this.#options.logger.warn('could not sign the record of leaving the swarm', { reason: revoked.failure.message });
-    // Give the departure announcement time to reach the others.
-    await this.#waitForBroadcast();
-  }
-
-  async #handOver(peer: RunningPeer, departure: Departure, withinMs: number): Promise<void> {
-    const { clock, logger } = this.#options;
-    // Nobody can be asked at this point, so copies get the time that there is.
-    const deadline = AbortSignal.timeout(stopHandoverMs);
-    const copies = succeeds(unlessAborted(handOverCopies(peer, clock, deadline), deadline));
-    const [isTakenOver] = await Promise.all([handOverVote(peer, { departure, withinMs, clock }), copies]);
-    if (isTakenOver) return;
-    logger.warn('no coordinator confirmed the departure of this voter; the others may lack a majority', {
-      departure,
-    });
-  }
-
-  #waitForBroadcast(): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.setTimer(200, resolve));
-  }
-
   async #open(membership: MembershipSet, founding: boolean, suspect: Failure | null = null): Promise<RunningPeer> {
     await this.#options.cleanup.end();
     await this.#options.bindPermissions(membership.swarm);
@@ -371,7 +302,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   /** Called when an admin's revocation of this machine arrives; stops participating immediately. */
   async #handleRemoval(membership: MembershipSet): Promise<void> {
     this.#removal = selfRemoved(membership, this.self);
-    this.#name ??= this.#nameIn(membership);
+    this.#name.fallBackTo(membership);
     this.#options.logger.warn('this machine was removed from its swarm');
     try {
       await this.#exclusively(async () => {
@@ -391,37 +322,18 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     before.abort();
   }
 
-  /** Stops the peer, if there is one, puts away what belonged to its swarm, and deletes the other members' part of it. */
+  /** Stops the peer, if there is one, and puts away what belonged to its swarm. */
   async #archive({ withKey = false, pausePlans = true, onStopped }: ArchiveOptions = {}): Promise<void> {
-    const { home, clock, logger, cleanup } = this.#options;
     const peer = this.current;
     // Otherwise a watched folder could submit another job while the peer stops.
     await peer?.plans.stop();
     const unfinished = peer && unfinishedJobs(peer);
-    this.#name = this.name;
+    this.#name.keepFrom(peer?.membership);
     await this.#close();
     // Otherwise a service or a consumer would wait, and serve the next swarm after a restart.
     this.#endSubscriptions();
     await onStopped?.();
-    const membership = peer?.membership ?? (await this.#storedMembership());
-    const at = membership === null ? (cleanup.begunAt ?? clock.wall()) : clock.wall();
-    if (membership !== null) {
-      // The name in the swarm that ends is newer.
-      await this.#options.chosenName.remove();
-      await this.#options.saveUndelivered(membership, peer);
-      await cleanup.begin(membership, at);
-    }
-    await archiveMembership(home, at, { withKey });
-    await detachPlans(home.plans, { pause: pausePlans, unfinished, logger });
-    await this.#options.bindPermissions(null);
-    await this.#options.onArchived();
-    await cleanup.finish();
-    this.#options.changes.changed();
-  }
-
-  async #storedMembership(): Promise<MembershipSet | null> {
-    const opened = await this.#options.openMembership(this.#options.home.root);
-    return opened.ok ? opened.value : null;
+    await closeMembership(this.#options, { peer, unfinished, withKey, pausePlans });
   }
 
   async #close(): Promise<void> {

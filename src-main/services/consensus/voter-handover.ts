@@ -9,7 +9,7 @@ import type { Replica } from '../replica/replica.ts';
 const pollMs = 50;
 
 /** The parts of the running peer that a handover uses. */
-interface DepartingPeer {
+export interface DepartingVoter {
   readonly self: NodeId;
   readonly replica: Replica;
   readonly network: Pick<PeerNetwork, 'peers'>;
@@ -22,7 +22,7 @@ interface DepartingPeer {
  * if no peer is connected.
  */
 export async function handOverVote(
-  peer: DepartingPeer,
+  peer: DepartingVoter,
   { departure, withinMs, clock }: { readonly departure: Departure; readonly withinMs: number; readonly clock: Clock },
 ): Promise<boolean> {
   if (!isVoter(peer) || !isConnected(peer)) return true;
@@ -35,14 +35,14 @@ export async function handOverVote(
   return true;
 }
 
-function isVoter({ self, replica }: DepartingPeer): boolean {
+function isVoter({ self, replica }: DepartingVoter): boolean {
   const { config } = replica.status();
   return config !== null && findVoter(config, self) !== undefined;
 }
 
-const isConnected = (peer: DepartingPeer): boolean => peer.network.peers().some((link) => link.connected);
+const isConnected = (peer: DepartingVoter): boolean => peer.network.peers().some((link) => link.connected);
 
-function hasCoordinatorWithout({ replica }: DepartingPeer, node: NodeId): boolean {
+function hasCoordinatorWithout({ replica }: DepartingVoter, node: NodeId): boolean {
   const { config, coordinator, ballot } = replica.status();
   if (config === null || findVoter(config, node) !== undefined) return false;
   return coordinator !== null && ballot?.config === config.id;

@@ -43,7 +43,7 @@ export async function withAnswers(peer: TasksDependencies, submission: CheckedSu
   if (error !== null) throw error;
   const answers = await answersForPlan(await Answers.for(peer, submission), submission);
   // Where views make the answer about the folder needless, the plan is not tied to it.
-  const ignoresFolder = viewChoiceOf(peer, submission)?.hasEveryMachine === true && !keepsWholeFolder(submission);
+  const ignoresFolder = viewChoiceOf(peer, submission)?.allWorkersHaveView === true && !keepsWholeFolder(submission);
   return { ...submission, answers: answers.filter(({ subject }) => !ignoresFolder || subject.type !== 'folder') };
 }
 
@@ -80,7 +80,7 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
   const located = expandOnAll(peer, await locateSubmission(given));
   const choice = viewChoiceOf(peer, located);
   // The job then runs on the machines that have a view, rather than stop for a question.
-  if (choice?.asks === false) return;
+  if (choice?.mayAskUser === false) return;
   const job = { argv: located.argv, tasks: [], paths: () => [], mayUseViews: choice !== null };
   const scope = located.project === undefined ? await scopeOf(peer, located, job) : 'project';
   if (scope === 'on-demand') return;

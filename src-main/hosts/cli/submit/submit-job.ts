@@ -1,3 +1,7 @@
+/**
+ * The command line's side of a submission: adds the caller's environment, asks the job's questions and shows progress. The call
+ * `tasks.submit` arrives in the node at `services/jobs/tasks-service.ts`.
+ */
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import { namingJob, submitJob, type Submitted } from '../../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';

@@ -1,6 +1,7 @@
 /**
  * The entry point for submitting a job. The files in `steps` plan, prepare, split, store and propose the job, and then
- * secure its inputs, in that order.
+ * secure its inputs, in that order. From there the job travels through the log: `jobs/assign` gives its tasks to workers, where
+ * `run/task-executor.ts` runs them.
  */
 import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { toFailure } from '../../../../shared/domain/failure.ts';

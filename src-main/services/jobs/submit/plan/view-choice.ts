@@ -9,13 +9,13 @@ import type { PossibleWorker } from './possible-workers.ts';
 
 export interface ViewChoice {
   /** Whether every machine that may run the job has a view. */
-  readonly hasEveryMachine: boolean;
-  /** The job is planned for views alone. Otherwise it is only if it cannot be planned for every machine. */
+  readonly allWorkersHaveView: boolean;
+  /** The job is planned for views alone. If false, that is the fallback for a job that cannot be planned for every machine. */
   readonly isRequired: boolean;
   /** Whether the user is asked which files travel, so that the machines without a view can take part. */
-  readonly asks: boolean;
-  /** The program reads only the files that it names. */
-  readonly isOfNoUse: boolean;
+  readonly mayAskUser: boolean;
+  /** The program reads only the files that the command names, so a view would have nothing to fetch. */
+  readonly readsOnlyNamedFiles: boolean;
 }
 
 /** Null if the job uses no view. */
@@ -25,21 +25,24 @@ export function viewChoiceFor(
   workers: readonly PossibleWorker[],
 ): ViewChoice | null {
   if (!workers.some(hasView) || !allowsView(submission) || jobUploads.contains(submission.cwd)) return null;
-  const hasEveryMachine = workers.every(hasView);
+  const allWorkersHaveView = workers.every(hasView);
   // In a project, the files that a command names are not sent for that reason.
-  const isOfNoUse = !submission.project && needsOnlyNamedFiles(submission);
+  const readsOnlyNamedFiles = !submission.project && needsOnlyNamedFiles(submission);
   return {
-    hasEveryMachine,
-    isRequired: hasEveryMachine && !isOfNoUse && !keepsWholeFolder(submission),
+    allWorkersHaveView,
+    isRequired: allWorkersHaveView && !readsOnlyNamedFiles && !keepsWholeFolder(submission),
     // Nobody is there when a stored plan runs.
-    asks: !hasEveryMachine && submission.canAsk === true && submission.answers === undefined,
-    isOfNoUse,
+    mayAskUser: !allWorkersHaveView && submission.canAsk === true && submission.answers === undefined,
+    readsOnlyNamedFiles,
   };
 }
 
 export const hasView = ({ attributes }: PossibleWorker): boolean => attributes.hasView === true;
 
-/** A plan that was stored with this answer may rely on the project's defaults, or on a wide folder's files. */
+/**
+ * Whether the submission has a stored answer that its folder travels. A schedule or workflow that was stored with this answer may rely on
+ * the project's defaults, or on a wide folder's files.
+ */
 export const keepsWholeFolder = (submission: CheckedSubmission): boolean =>
   storedAnswerOf(submission)?.travels === true;
 

@@ -34,24 +34,25 @@ export async function planJob(
 ): Promise<SubmissionPlan> {
   const job = await resolveJob(peer, submission, messages);
   const workers = possibleWorkersFor(peer, job.requestedSpec);
-  const plan = await planFor(peer, job, workers, submitting);
+  const plan = await planForWorkers(peer, job, workers, submitting);
   // Tasks on this machine need no copies.
   return workers.every(({ node }) => node === peer.self) ? plan : withCopies(peer, plan);
 }
 
-async function planFor(
+/** Chooses among three plans: without views (`runStages`), for workers with and without one, and for views alone (`planOnDemand`). */
+async function planForWorkers(
   peer: SubmissionPlanDependencies,
   job: ResolvedJob,
   workers: readonly PossibleWorker[],
   submitting: Submitting | undefined,
 ): Promise<SubmissionPlan> {
   const choice = job.rules.mapsPaths ? viewChoiceFor(peer, job.submission, workers) : null;
-  const chosen = environmentWorkers(job.submission, workers, { self: peer.self, mayUseViews: choice !== null });
-  if (chosen !== null) {
-    const planned = chosen.isFetched
-      ? planOnDemand(peer, job, chosen.able, submitting)
+  const environment = environmentWorkers(job.submission, workers, { self: peer.self, mayUseViews: choice !== null });
+  if (environment !== null) {
+    const planned = environment.isFetched
+      ? planOnDemand(peer, job, environment.able, submitting)
       : runStages(peer, job, submitting);
-    return onlyWithEnvironment(await planned, chosen, workers);
+    return onlyWithEnvironment(await planned, environment, workers);
   }
   if (choice === null) return runStages(peer, job, submitting);
   const forAll = choice.isRequired ? null : await planForEveryMachine(peer, job, choice, submitting);
@@ -62,26 +63,30 @@ async function planFor(
 async function planForEveryMachine(
   peer: SubmissionPlanDependencies,
   job: ResolvedJob,
-  { asks, isOfNoUse, hasEveryMachine }: ViewChoice,
+  { mayAskUser, readsOnlyNamedFiles, allWorkersHaveView }: ViewChoice,
   submitting: Submitting | undefined,
 ): Promise<SubmissionPlan | null> {
-  const isDecided = keepsWholeFolder(job.submission);
+  const mustSendFolder = keepsWholeFolder(job.submission);
   // This comes before any question, whose answer would make no difference.
-  if (!isDecided && (await typedPathsOf(job, [])).leavesFolder) return null;
+  if (!mustSendFolder && (await typedPathsOf(job, [])).leavesFolder) return null;
   const plan = await runStages(peer, { ...job, mayUseViews: true }, submitting).catch((error: unknown) => {
     const code = error instanceof FailureError ? error.failure.code : undefined;
-    if (code === 'bad-input' || (code === 'needs-answer' && !asks)) return null;
+    if (code === 'bad-input' || (code === 'needs-answer' && !mayAskUser)) return null;
     throw error;
   });
+  // `runStages` may itself have changed to a plan for views alone.
   if (plan === null || plan.job.isOnDemand === true) return plan;
   const typed = await typedPathsOf(plan.job, plan.items);
-  if (!isDecided && (typed.leavesFolder || (hasEveryMachine && plan.job.mode.sendsFolder))) return null;
-  if (isOfNoUse && !typed.leavesFolder) return plan;
+  if (!mustSendFolder && (typed.leavesFolder || (allWorkersHaveView && plan.job.mode.sendsFolder))) return null;
+  if (readsOnlyNamedFiles && !typed.leavesFolder) return plan;
   const view = await planView(peer, plan, typed);
-  const isAnswered = job.mode.sendsFolder ? job.submission.isProjectAnswered === true : plan.job.mode.sendsFolder;
-  return { ...plan, view: isAnswered && !isDecided ? await withProjectOnDemand(view, plan) : view };
+  const isProjectByAnswer = job.mode.sendsFolder
+    ? job.submission.isProjectAnswered === true
+    : plan.job.mode.sendsFolder;
+  return { ...plan, view: isProjectByAnswer && !mustSendFolder ? await withProjectOnDemand(view, plan) : view };
 }
 
+/** Plans for workers with a view alone. A file that is not sent ahead is fetched when the task opens it, within `view.scope`. */
 async function planOnDemand(
   peer: SubmissionPlanDependencies,
   job: ResolvedJob,
@@ -90,11 +95,12 @@ async function planOnDemand(
 ): Promise<SubmissionPlan> {
   const plan = await runStages(peer, { ...job, isOnDemand: true }, submitting);
   const view = await planView(peer, plan, await typedPathsOf(plan.job, plan.items));
-  const isAnswered = job.submission.isProjectAnswered === true && !keepsWholeFolder(job.submission);
-  const narrowed = isAnswered && job.mode.sendsFolder ? await withProjectOnDemand(view, plan) : view;
+  const isProjectByAnswer = job.submission.isProjectAnswered === true && !keepsWholeFolder(job.submission);
+  const narrowed = isProjectByAnswer && job.mode.sendsFolder ? await withProjectOnDemand(view, plan) : view;
   return onlyInViews({ ...plan, view: narrowed }, workers);
 }
 
+/** Starts again if selecting the inputs shows that the job must run in views, or as a project. */
 async function runStages(
   peer: SubmissionPlanDependencies,
   job: ResolvedJob,

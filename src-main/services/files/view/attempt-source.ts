@@ -56,7 +56,7 @@ export interface AttemptSourceOptions {
   readonly ownChanges: OwnChanges | null;
   readonly userFiles: Pick<UserFiles, 'areOpenDatabases'>;
   readonly clock: Pick<Clock, 'wall'>;
-  /** Judges the task's changes with this source, and records them. Absent if the attempt may change nothing. */
+  /** Judges the task's changes with this source, and records them (`jobs/inputs/accept-changes.ts`). Absent if the attempt may change nothing. */
   readonly accept?: (source: AttemptSource, changes: ReportedChanges, signal: AbortSignal) => Promise<Staying>;
   /** Withdraws the attempt's question. The signal of a call only ends the wait for it, so that a lost link does not ask twice. */
   readonly ended: AbortSignal;
@@ -164,7 +164,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     );
     const location = { path: toViewPath(local), local };
     const facts = { isFolder: stats?.isDirectory() ?? isFolder, isNew: stats === null };
-    if (await this.#isAllowed(location, 'change', facts, { program, signal })) {
+    if (await this.#obtainConsent(location, 'change', facts, { program, signal })) {
       // The task has taken the file for missing, so its own version would lose what the file holds.
       if (this.served.withheld.get(local) === 'setting')
         throw failureError(
@@ -174,7 +174,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
         );
       return location;
     }
-    const verdict = this.#judge(location, 'change', facts);
+    const verdict = this.#verdictFor(location, 'change', facts);
     return verdict.action === 'absent' ? verdict.reason : 'declined';
   }
 
@@ -231,7 +231,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   }
 
   #exists(found: Found): boolean {
-    const verdict = this.#judge(found, 'exists', { isFolder: found.entry.type === 'folder' });
+    const verdict = this.#verdictFor(found, 'exists', { isFolder: found.entry.type === 'folder' });
     if (verdict.action === 'absent') this.served.addWithheld(found.local, verdict.reason);
     return verdict.action === 'send';
   }
@@ -240,7 +240,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const folder = await this.#folderAt(path);
     if (folder === null) return [];
     // The drives of Windows are not listed: one that is disconnected would take minutes.
-    if (folder.local === '' || !(await this.#isAllowed(folder, 'list', { isFolder: true }, asker))) return null;
+    if (folder.local === '' || !(await this.#obtainConsent(folder, 'list', { isFolder: true }, asker))) return null;
     if (asker !== null) this.#wantedFolders.add(path);
     const all = await this.#files.entriesOf(folder);
     const entries = await filterInTurns(all, (found) => this.#exists(found));
@@ -259,13 +259,13 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
       // The task has seen the file, so it is gone unless an answer hides it now. Only the path decides, or this would betray hidden files.
       const folder = this.#folders.get(parentOf(path));
       const local = folder ? consent.disk.localPathIn(folder, nameOf(path)) : null;
-      if (local !== null && this.#judge({ path, local }, 'exists', {}).action === 'absent') return null;
+      if (local !== null && this.#verdictFor({ path, local }, 'exists', {}).action === 'absent') return null;
       throw this.#files.deleted(consent.disk.localPathOf(path) ?? path);
     }
     const file = await this.#files.unchanged(found, version);
     const kind = await this.secretKindOf(file, version);
     const facts = { isFolder: false, isSecret: kind !== null, isKey: kind === 'key' };
-    if (!(await this.#isAllowed(file, 'open', facts, asker))) return null;
+    if (!(await this.#obtainConsent(file, 'open', facts, asker))) return null;
     await this.#checkDatabase(file);
     this.#granted.set(path, { file, version });
     return file;
@@ -283,14 +283,20 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     this.served.openDatabases.add(local);
   }
 
-  #judge(location: Location, access: Access, known: Partial<ConsentFacts>): Verdict {
+  #verdictFor(location: Location, access: Access, known: Partial<ConsentFacts>): Verdict {
     const { consent, worker } = this.#options;
     const facts = { ...consent.factsOf(location, known.isFolder === true, worker), ...known, access };
     return verdictOf(this.#unanswered.has(location.path) ? { ...facts, isSomebodyThere: false } : facts);
   }
 
-  async #isAllowed(location: Location, access: Access, known: Partial<ConsentFacts>, asker: Asker): Promise<boolean> {
-    const judge = (): Verdict => this.#judge(location, access, known);
+  /** Whether the access is allowed. If the rules call for a question and there is an `asker`, waits for the user's answer. */
+  async #obtainConsent(
+    location: Location,
+    access: Access,
+    known: Partial<ConsentFacts>,
+    asker: Asker,
+  ): Promise<boolean> {
+    const judge = (): Verdict => this.#verdictFor(location, access, known);
     for (;;) {
       const verdict = judge();
       if (verdict.action === 'send') return true;

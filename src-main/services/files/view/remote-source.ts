@@ -1,4 +1,7 @@
-/** The source of a view on a worker, which asks the submitter. Only what the submitter has said makes a file missing or denied. */
+/**
+ * The source of a view on a worker, which asks the submitter. Only what the submitter has said makes a file missing or denied.
+ * Its requests arrive at `source-server.ts`.
+ */
 import { failureError, FailureError, fallbackOnFailure, toResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { Text } from '../../../../shared/language/message.ts';

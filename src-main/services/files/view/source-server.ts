@@ -1,4 +1,7 @@
-/** Answers the requests of workers' views from the sources of their attempts. */
+/**
+ * Answers the requests of workers' views from the sources of their attempts.
+ * `remote-source.ts` sends the requests, and `jobs/inputs/job-views.ts` supplies an `AttemptSource` for each attempt.
+ */
 import { inBatches } from '../../../../shared/domain/collections.ts';
 import { FailureError, makeFailure, toFailure } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';

@@ -1,4 +1,8 @@
-/** The submitter's answer to a worker that reports the changes in a task's view. */
+/**
+ * The submitter's answer to a worker that reports the changes in a task's view.
+ * The report comes before the files' contents, and changes nothing in the user's folder. What is accepted is recorded, and
+ * `files/results/placing/task-results.ts` joins that record with the results when they are delivered.
+ */
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';

@@ -1,4 +1,7 @@
-/** The submitter's side of its jobs' views: one consent for each job, and one source for each live attempt. */
+/**
+ * The submitter's side of its jobs' views: one consent for each job, and one source for each live attempt.
+ * These are the file systems in which tasks run, and have nothing to do with the status that `jobs/views` shows to users.
+ */
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
@@ -54,6 +57,7 @@ export class JobViews {
 
   constructor(options: JobViewsOptions) {
     this.#options = options;
+    // It registers the handlers of the workers' requests.
     new SourceServer({ ...options, sourceOf: (...attempt) => this.sourceOf(...attempt) });
   }
 

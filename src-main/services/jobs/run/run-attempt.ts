@@ -19,7 +19,7 @@ export interface PhaseContexts {
 }
 
 /**
- * Runs one admitted attempt, from fetching its inputs to delivering its outputs. Expected failures are returned as outcomes, not
+ * Runs one admitted attempt, from fetching its inputs to uploading its outputs. Expected failures are returned as outcomes, not
  * thrown. `signal` stops it early.
  */
 export async function runAttempt(

@@ -55,7 +55,7 @@ export interface ResultUploaderOptions {
   readonly defer?: (work: AttemptWork, outputs: StoredOutputs, hold: BlobPin) => Promise<OutputSummary | null>;
 }
 
-/** Uploads an attempt's outputs from the worker to the submitter. */
+/** Uploads an attempt's outputs from the worker to the submitter, where `ResultDownloader` receives them. */
 export class ResultUploader {
   readonly #options: ResultUploaderOptions;
   readonly #uploads = new ConcurrencyLimiter(concurrentResultUploadsMax);

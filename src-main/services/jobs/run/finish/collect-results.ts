@@ -1,4 +1,8 @@
-/** Turns the changes of a task whose command has ended into stored results. */
+/**
+ * Turns the changes of a task whose command has ended into stored results.
+ * A task in a view first reports its changes to the submitter, where `jobs/inputs/accept-changes.ts` judges them. `return-outputs.ts`
+ * then uploads the results.
+ */
 import { makeFailure } from '../../../../../shared/domain/failure.ts';
 import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
 import type { AbsentEntry, JobManifest, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
@@ -37,31 +41,31 @@ export async function collectResults(
   if (exit.hasNoResult === true) return { entries: [], remarks: [], unreturnable: [] };
   const { mode, closedView } = folder;
   const { statReader } = store;
-  const isCarriedOut = hasSucceeded || mode.keepsChangesOfFailure;
+  const appliesChanges = hasSucceeded || mode.keepsChangesOfFailure;
   const returnsCreated = spec.createdFiles === true;
-  const besidesCreated = manifest.returnsEdits === true && isCarriedOut ? 'edits' : 'nothing';
+  const besidesCreated = manifest.returnsEdits === true && appliesChanges ? 'edits' : 'nothing';
   const alsoReturns = returnsCreated ? 'everything' : besidesCreated;
-  const rules: ResultRules = { alsoReturns, listsAbsent: isCarriedOut, mayMove: !mode.runsInWorkspace };
+  const rules: ResultRules = { alsoReturns, listsAbsent: appliesChanges, mayMove: !mode.runsInWorkspace };
 
   const inputs = [...manifest.shared, ...own];
   const isSelected = outputMatcherOf(spec.outputs, item);
-  const view =
+  const viewChanges =
     closedView && new ViewChanges(closedView, { inputs, alsoReturns, isSelected, isList: taskCount > 1, statReader });
-  await using _ = await view?.writeTails();
+  await using _tails = await viewChanges?.writeTails();
   const ifUnmatched = mode.needsEveryOutput ? 'fail' : 'remark';
   const scanned = await folder.diff({
     patterns: elementsOf(item).flatMap((element) => spec.outputs.map((pattern) => expandPattern(pattern, element))),
     ifUnmatched: hasSucceeded ? ifUnmatched : 'ignore',
-    isMatchedElsewhere: (pattern) => view?.hasUnfetchedOutput(pattern) === true,
+    isMatchedElsewhere: (pattern) => viewChanges?.hasUnfetchedOutput(pattern) === true,
     followsLinksOutside: mode.followsOutputLinks && !isConfined,
     aliases: folder.submitterPaths,
   });
 
   // Results that go into the folder of a failed task change none of the user's files.
-  if (hasSucceeded) await view?.report(signal);
-  else if (mode.placesFailedResults) await view?.reportIfAccepted(signal);
-  if (hasSucceeded && spec.handOn !== undefined) view?.checkHandOn(spec.handOn);
-  const changes = (await view?.addTo(scanned)) ?? scanned;
+  if (hasSucceeded) await viewChanges?.report(signal);
+  else if (mode.placesFailedResults) await viewChanges?.reportIfAccepted(signal);
+  if (hasSucceeded && spec.handOn !== undefined) viewChanges?.checkHandOn(spec.handOn);
+  const changes = (await viewChanges?.addTo(scanned)) ?? scanned;
   // `git stash` would take the user's edits away, and keep them on this machine.
   if (
     changes.hasChangedRepository === true &&
@@ -77,7 +81,7 @@ export async function collectResults(
   const taken = strays.length > 0 ? [] : (exit.takenInputs?.among({ ...changes, deleted }) ?? []);
   const staying = [...changes.staying, ...strays, ...taken];
   const results = await storeResults({ ...changes, deleted, staying }, rules, { store, hold });
-  if (view !== null) return { ...results, isReported: view.isReported };
+  if (viewChanges !== null) return { ...results, isReported: viewChanges.isReported };
   return withWrittenAbove(results, { folder: folder.path, attempt, startedAt, returnsCreated, statReader });
 }
 

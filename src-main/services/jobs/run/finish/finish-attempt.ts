@@ -30,7 +30,7 @@ interface EndedTask extends PreparedTask {
   readonly startedAtMonotonic: number;
 }
 
-/** Decides the outcome of a task whose command has ended, and delivers its files. */
+/** Decides the outcome of a task whose command has ended, and uploads its files. */
 export async function finishAttempt(
   work: AttemptWork,
   task: EndedTask,

@@ -1,4 +1,8 @@
-/** Delivers the results of a task to the submitter or to a later workflow step, and decides the outcome on the way. */
+/**
+ * Sends the results of a task to the submitter or to a later workflow step, and decides the outcome on the way.
+ * `ResultUploader` sends them to the submitter's `ResultDownloader`, which only stores them. They reach the user's folder once the log has
+ * the attempt's end; see `files/results/result-delivery.ts`.
+ */
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, type Failure } from '../../../../../shared/domain/failure.ts';
 import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
@@ -28,7 +32,7 @@ interface EndedProcess extends EndedCommand {
   readonly wasDiskFull: boolean;
 }
 
-/** Returns the attempt's end. A task that has failed or was cancelled still delivers the files that it has produced so far. */
+/** Returns the attempt's end. A task that has failed or was cancelled still sends the files that it has produced so far. */
 export async function returnOutputs(
   work: AttemptWork,
   ended: EndedProcess,
@@ -67,7 +71,7 @@ export async function returnOutputs(
     await returnPartialResults(work, ended, context, signal, results);
     return broken(unreturnedMessage(results.unreturnable), false);
   }
-  return { outcome, outputs: await deliver(work, ended, context, signal, results) };
+  return { outcome, outputs: await sendResults(work, ended, context, signal, results) };
 }
 
 function failureOf(error: unknown): Failure | ChangesRefusedError {
@@ -100,8 +104,8 @@ async function endWithoutResults(
   return broken(message, !isTasksFault && mayWorkElsewhere(failure));
 }
 
-/** Delivers the results of a task that has succeeded. */
-async function deliver(
+/** Sends the results of a task that has succeeded. */
+async function sendResults(
   work: AttemptWork,
   { folder, manifest, exit, hold }: EndedProcess,
   context: FinishContext,

@@ -83,13 +83,14 @@ export async function refreshTask(
 
 async function prepareWith(
   work: AttemptWork,
-  { manifest: whole, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
+  { manifest: fullManifest, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
   pin: BlobPin,
   machine: PrepareContext,
   signal: AbortSignal,
 ): Promise<PreparedTask | AttemptEnd> {
-  const view = await machine.viewFor(whole);
-  const manifest = view === null ? whole : manifestInView(whole);
+  const view = await machine.viewFor(fullManifest);
+  const manifest = view === null ? fullManifest : manifestInView(fullManifest);
+  // The view is not open yet. This launcher opens it for each process that it starts in the task's folder.
   const context = view === null ? machine : { ...machine, launcher: machine.launcherIn(view) };
   const allInputs = [...manifest.shared, ...own];
   const invalidReason = findUnsupportedPath(allInputs);
@@ -97,23 +98,12 @@ async function prepareWith(
 
   const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
   const { PATH = process.env['PATH'] ?? '' } = variables;
-  const {
-    folders = [],
-    shadowing = [],
-    others = manifest.ownPrograms,
-  } = manifest.ownPrograms !== undefined && view?.isRoot === true && context.mayMapRoots()
-    ? await ownScriptsInView(manifest.ownPrograms, view.details.home, { PATH })
-    : {};
-  if (shadowing.length > 0)
-    view?.blockPrograms(
-      shadowing.map(({ name }) => name),
-      folders,
-    );
+  const { scriptFolders, others } = await exposeOwnScripts(manifest, view, PATH, context);
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
     ...(await localeVariablesFor(manifest.locale, context.locales)),
     ...variables,
-    ...(folders.length > 0 && { PATH: [...folders, PATH].join(':') }),
+    ...(scriptFolders.length > 0 && { PATH: [...scriptFolders, PATH].join(':') }),
   };
   const place = { hasView: view !== null, isSubmitter: work.submitter === context.self };
   const ownPath = place.isSubmitter && others !== undefined && { PATH: await pathWithOwnPrograms(others, PATH) };
@@ -146,4 +136,22 @@ async function prepareWith(
     return await run(launcher);
   };
   return { ...task, own, folder, complete };
+}
+
+/**
+ * Lets a task whose root is its view run the submitter's own scripts, and blocks this machine's programs of the same names. Returns the
+ * folders that go first in its PATH, and the submitter's other programs, which this machine must have itself.
+ */
+async function exposeOwnScripts(
+  { ownPrograms }: JobManifest,
+  view: TaskView | null,
+  PATH: string,
+  context: PrepareContext,
+): Promise<{ readonly scriptFolders: readonly string[]; readonly others: JobManifest['ownPrograms'] }> {
+  if (ownPrograms === undefined || view?.isRoot !== true || !context.mayMapRoots())
+    return { scriptFolders: [], others: ownPrograms };
+  const { folders, shadowing, others } = await ownScriptsInView(ownPrograms, view.details.home, { PATH });
+  const blockedNames = shadowing.map(({ name }) => name);
+  if (blockedNames.length > 0) view.blockPrograms(blockedNames, folders);
+  return { scriptFolders: folders, others };
 }

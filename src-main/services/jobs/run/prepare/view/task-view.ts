@@ -1,4 +1,14 @@
-/** One attempt's view. It lies over the task's folder while the command runs, and is closed when the command has ended. */
+/**
+ * One attempt's view. It lies over the task's folder while the command runs, and is closed when the command has ended.
+ *
+ * 1. `prepare-task.ts` gives the attempt a launcher with the runner of `wrapRunner`.
+ * 2. `execute/run-process.ts` calls `beginCommand` and starts the command. That opens the view, through the driver in `adapters/view`.
+ * 3. The driver calls the source for each file that the command opens; see `task-views.ts`.
+ * 4. When the command exits, the view is closed and its journal is left in `closed`. `finish/collect-results.ts` reads it as the task
+ *    folder's `closedView`.
+ *
+ * A set-up that runs before the command gets a view of its own in the same way, after `beginSetup`.
+ */
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { ok, unwrapResult, type Failure, type Result } from '../../../../../../shared/domain/failure.ts';
@@ -12,7 +22,9 @@ import type {
   ProcessExit,
   ProcessRequest,
   RunningProcess,
+  StrayFile,
 } from '../../../../../ports/process-runner.ts';
+import type { ViewJournal } from '../../../../../ports/view-journal.ts';
 import { emptySource, type ViewSource } from '../../../../../ports/view-source.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
@@ -54,6 +66,12 @@ interface OpenView {
   readonly localPathOf: (path: string) => string;
 }
 
+interface EndedProcess {
+  readonly taskFolder: string;
+  readonly argv: readonly string[];
+  readonly exit: ProcessExit;
+}
+
 /** How long a stopped task's view may wait for the submitter, to complete the files that the task has edited. */
 const stoppedCloseMs = 5_000;
 /** A few names are enough to tell that a deleted input may have gone there. */
@@ -67,8 +85,10 @@ export class TaskView implements AsyncDisposable {
   failure: Failure | null = null;
   readonly #options: TaskViewOptions;
   readonly #temporary: string[] = [];
+  /** Null until `beginSetup` or `beginCommand` sets it. Processes start without a view until then. */
   #taskFolder: string | null = null;
-  #isSetUp = false;
+  /** False while the processes are those of a set-up. */
+  #hasCommandBegun = false;
   #blocked: BlockedPrograms | null = null;
 
   constructor(options: TaskViewOptions) {
@@ -105,7 +125,7 @@ export class TaskView implements AsyncDisposable {
   /** The next process is the task's command. */
   beginCommand(taskFolder: string): void {
     this.#taskFolder = taskFolder;
-    this.#isSetUp = true;
+    this.#hasCommandBegun = true;
   }
 
   /** The command finds these programs in the folders `after`, or not at all. The names must not be paths. */
@@ -132,14 +152,15 @@ export class TaskView implements AsyncDisposable {
     taskFolder: string,
     homeUse: HomeUse | undefined,
   ): Promise<Result<RunningProcess>> {
-    const files = await this.#makeFolder(taskFolder);
-    const request = this.#blocked === null ? given : withBlockedPrograms(given, this.#blocked, join(files, 'blocked'));
+    const scratchRoot = await this.#makeScratchRoot(taskFolder);
+    const request =
+      this.#blocked === null ? given : withBlockedPrograms(given, this.#blocked, join(scratchRoot, 'blocked'));
     const folders = request.folders?.filter((folder) => folder !== taskFolder) ?? [];
     const mounts = request.mounts?.filter(({ folder }) => folder !== taskFolder) ?? [];
     // A set-up keeps the home that it has without a view, since what it installs may lead there.
     const { details } = this.#options;
-    const caches = this.#isSetUp ? (homeUse ?? { caches: `/${details.home}` }) : undefined;
-    const open = await this.#open(taskFolder, files, [...folders, ...mounts.map(({ path }) => path)], caches);
+    const caches = this.#hasCommandBegun ? (homeUse ?? { caches: `/${details.home}` }) : undefined;
+    const open = await this.#open(taskFolder, scratchRoot, [...folders, ...mounts.map(({ path }) => path)], caches);
     const { view } = open;
     const inView = {
       ...request,
@@ -147,11 +168,11 @@ export class TaskView implements AsyncDisposable {
       cwd: '/',
       entersFolder: join(this.pathOf(taskFolder), relative(taskFolder, request.cwd)),
       env: { ...request.env, ...view.env },
-      ...this.#showing(view, mounts),
+      ...this.#sandboxMountsFor(view, mounts),
     };
     const home = join(this.prefixFor(taskFolder), '/', details.home);
     const started = await runner
-      .start(caches === undefined ? inView : withHome(inView, home, homeUse, files))
+      .start(caches === undefined ? inView : withHome(inView, home, homeUse, scratchRoot))
       .catch(async (error: unknown) => {
         await view.discard();
         throw error;
@@ -169,15 +190,15 @@ export class TaskView implements AsyncDisposable {
   }
 
   /** How a sandbox shows the view. That of a set-up has only the job's folder of it. */
-  #showing({ path }: FileView, mounts: readonly FolderMount[]): Pick<ProcessRequest, 'mounts' | 'root'> {
+  #sandboxMountsFor({ path }: FileView, mounts: readonly FolderMount[]): Pick<ProcessRequest, 'mounts' | 'root'> {
     if (!this.isRoot) return { mounts: [...mounts, { folder: path, path }] };
-    if (this.#isSetUp) return { mounts, root: path };
+    if (this.#hasCommandBegun) return { mounts, root: path };
     const { folder } = this.details;
     return { mounts: [...mounts, { folder: join(path, folder), path: `/${folder}` }] };
   }
 
   /** The view moves files between this folder and the task's. */
-  async #makeFolder(taskFolder: string): Promise<string> {
+  async #makeScratchRoot(taskFolder: string): Promise<string> {
     const { root } = this.#options.attempt;
     const isSameDisk = dirname(taskFolder) === root || statSync(root).dev === statSync(taskFolder).dev;
     const folder = await makeTemporaryFolder('view', isSameDisk ? root : dirname(taskFolder));
@@ -185,7 +206,7 @@ export class TaskView implements AsyncDisposable {
     return folder;
   }
 
-  async #open(taskFolder: string, files: string, mounted: readonly string[], caches?: Caches): Promise<OpenView> {
+  async #open(taskFolder: string, scratchRoot: string, mounted: readonly string[], caches?: Caches): Promise<OpenView> {
     const { details, places, driver, mountPoints, nameFor, source, setupFiles } = this.#options;
     const folders = (paths: readonly string[]) => paths.map((path) => [path, { type: 'folder' }] as const);
     const requested = mountPoints === null ? [] : mounted.map((path) => path.slice(1));
@@ -194,15 +215,15 @@ export class TaskView implements AsyncDisposable {
     const home = caches === undefined ? null : new HomeInView(details, caches, places, [...points.keys()]);
     const fixed = new Map([...folders([details.home, temporaryFolder]), ...(home?.entries ?? []), ...points]);
 
-    const backing = join(files, 'root');
-    const scratch = join(files, 'scratch');
+    const backing = join(scratchRoot, 'root');
+    const scratch = join(scratchRoot, 'scratch');
     for (const folder of [backing, scratch]) mkdirSync(folder, 0o755);
     const opened = await driver.open({
       backing,
       scratch,
       fixed,
       name: nameFor(taskFolder),
-      source: this.#isSetUp ? await source() : (setupFiles?.within(await source()) ?? emptySource),
+      source: this.#hasCommandBegun ? await source() : (setupFiles?.within(await source()) ?? emptySource),
       taskFolder: { path: details.folder, local: taskFolder },
     });
     const localPathOf = (path: string): string =>
@@ -215,23 +236,25 @@ export class TaskView implements AsyncDisposable {
     return { view: unwrapResult(opened), fixed: fixedPaths, home, localPathOf };
   }
 
-  async #close(
-    { view, fixed, home, localPathOf }: OpenView,
-    taskFolder: string,
-    argv: readonly string[],
-    exit: ProcessExit,
-  ): Promise<ProcessExit> {
-    const { details, places, isSingleTask, receiver, setupFiles } = this.#options;
-    const closed = await this.#closeUnlessStopped(view);
+  /** Returns the exit of the process, or that of a killed one if the view has failed. */
+  async #close(open: OpenView, taskFolder: string, argv: readonly string[], exit: ProcessExit): Promise<ProcessExit> {
+    const closed = await this.#closeUnlessStopped(open.view);
     if (!closed.ok) return this.#fail(exit, closed.failure);
-    if (!this.#isSetUp) {
-      const refusal = setupFiles?.refusalOf(closed.value.changes) ?? null;
-      return refusal === null ? exit : this.#fail(exit, refusal);
-    }
+    if (this.#hasCommandBegun) return this.#recordChanges(open, closed.value, { taskFolder, argv, exit });
+    const refusal = this.#options.setupFiles?.refusalOf(closed.value.changes) ?? null;
+    return refusal === null ? exit : this.#fail(exit, refusal);
+  }
 
+  /** Keeps the command's changes to the home's caches, and sets `closed` to those that go to the submitter. */
+  async #recordChanges(
+    { fixed, home, localPathOf }: OpenView,
+    fullJournal: ViewJournal,
+    { taskFolder, argv, exit }: EndedProcess,
+  ): Promise<ProcessExit> {
+    const { details, places, isSingleTask, receiver } = this.#options;
     const isFixed = (path: string): boolean => fixed.has(path);
     const isUsersData = (path: string): boolean => home?.isUsersData(path) === true;
-    const { returned, inCaches, strays, droppedTemporary } = sortOutChanges(closed.value.changes, {
+    const { returned, inCaches, strays, droppedTemporary } = sortOutChanges(fullJournal.changes, {
       places,
       isFixed,
       isUsersData,
@@ -239,7 +262,7 @@ export class TaskView implements AsyncDisposable {
     });
     const kept = await home?.keep(inCaches, localPathOf);
     if (kept?.ok === false) return this.#fail(exit, kept.failure);
-    const journal = { ...closed.value, changes: returned };
+    const journal = { ...fullJournal, changes: returned };
     const unreturned = home?.unreturnedOf(inCaches) ?? [];
     this.closed = {
       details,
@@ -250,10 +273,7 @@ export class TaskView implements AsyncDisposable {
       localPathOf,
       prefix: this.prefixFor(taskFolder),
     };
-    if (strays.length === 0) return exit;
-    const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
-    const leftInTemporary = [...strays.slice(0, straysMax), ...(exit.leftInTemporary ?? [])];
-    return { ...exit, leftInTemporary, ...(lostResult !== undefined && { lostResult }) };
+    return withStrayFiles(exit, strays, argv);
   }
 
   #fail(exit: ProcessExit, failure: Failure): ProcessExit {
@@ -276,4 +296,12 @@ export class TaskView implements AsyncDisposable {
       clearTimeout(timer);
     }
   }
+}
+
+/** Adds the files that the command has left in the worker's own places, and the first of them that it names as a result. */
+function withStrayFiles(exit: ProcessExit, strays: readonly StrayFile[], argv: readonly string[]): ProcessExit {
+  if (strays.length === 0) return exit;
+  const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
+  const leftInTemporary = [...strays.slice(0, straysMax), ...(exit.leftInTemporary ?? [])];
+  return { ...exit, leftInTemporary, ...(lostResult !== undefined && { lostResult }) };
 }

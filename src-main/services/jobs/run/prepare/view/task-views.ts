@@ -1,4 +1,10 @@
-/** Gives the attempts on this machine their views. */
+/**
+ * Gives the attempts on this machine their views.
+ *
+ * A file that a task opens is asked of the view's *source*, which is put together here. A call passes `withoutOwnPlaces`, `FetchedBlocks`
+ * (a cache) and `RemoteSource`, which sends it to the submitter. A task on the submitter itself calls its `AttemptSource` in place of the
+ * last two.
+ */
 import { basename, dirname } from 'node:path';
 import type { NodeId } from '../../../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../../../shared/domain/task.ts';
@@ -53,16 +59,16 @@ interface ViewedAttempt {
 }
 
 /** What a source knows without its submitter. */
-type Known = Pick<RemoteSourceOptions, 'names' | 'project' | 'copies' | 'isConnected'>;
+type OfflineAnswers = Pick<RemoteSourceOptions, 'names' | 'project' | 'copies' | 'isConnected'>;
 
 /** What all tasks of a job share. */
-interface Prepared {
+interface SharedByJob {
   readonly places: OwnPlaces;
   readonly setupFiles: SetupFiles | null;
-  readonly known: Known;
+  readonly offlineAnswers: OfflineAnswers;
 }
 
-const prepared = new WeakMap<ViewDetails, Prepared>();
+const sharedByJob = new WeakMap<ViewDetails, SharedByJob>();
 
 export class TaskViews {
   readonly #options: TaskViewsOptions;
@@ -85,10 +91,10 @@ export class TaskViews {
     const { self, machineViews, connected } = this.#options;
     const { view: details } = manifest;
     if (details === undefined || !(await machineViews.isAvailable())) return null;
-    const { places, setupFiles, known } = prepared.getOrInsertComputed(details, () => ({
+    const { places, setupFiles, offlineAnswers } = sharedByJob.getOrInsertComputed(details, () => ({
       places: new OwnPlaces(details),
       setupFiles: work.spec.setup === undefined ? null : SetupFiles.of(manifest),
-      known: {
+      offlineAnswers: {
         names: details.names === undefined ? null : new NameHashes(details.names),
         project: details.unsent && new SentProject(details.folder, details.unsent),
       },
@@ -98,7 +104,7 @@ export class TaskViews {
     const mountPoints = isConfined ? await this.#mountPointsAround(details, runsInWorkspace) : null;
     const name = this.#takeName();
     const copies = details.copies && new TypedCopies(details.copies, blobs);
-    const openSource = () => this.#sourceOf(work, { ...known, copies, isConnected }, onWaiting);
+    const openSource = () => this.#sourceOf(work, { ...offlineAnswers, copies, isConnected }, onWaiting);
     return new TaskView({
       details,
       places,
@@ -118,14 +124,21 @@ export class TaskViews {
 
   async #sourceOf(
     work: AttemptWork,
-    known: Known,
+    offlineAnswers: OfflineAnswers,
     onWaiting: ViewedAttempt['onWaiting'],
   ): Promise<ViewSource & ChangeReceiver> {
     const { self, replica, rpc, jobViews, nameOf } = this.#options;
     const { key, submitter } = work;
     if (submitter !== self) {
       const submitterName = nameOf(submitter);
-      const remote = new RemoteSource({ ...known, work, rpc, onWaiting, submitterName, limiter: this.#limiter });
+      const remote = new RemoteSource({
+        ...offlineAnswers,
+        work,
+        rpc,
+        onWaiting,
+        submitterName,
+        limiter: this.#limiter,
+      });
       return { ...this.#fetched.share(submitter, remote), report: (...changes) => remote.report(...changes) };
     }
     const job = replica.state().tasks.job(key.job);

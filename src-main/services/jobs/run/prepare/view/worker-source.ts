@@ -3,8 +3,8 @@ import { childOf } from '../../../../files/view/view-paths.ts';
 import type { OwnPlaces } from './own-places.ts';
 
 /**
- * Keeps from the submitter what it need not be asked, so that the task goes on without it. `isConnected` spares the task the wait for
- * what it does not need yet.
+ * Wraps a source so that the paths which `places` hides count as missing, without a request to the submitter. While `isConnected` is
+ * false, no folder is listed ahead of need, so that the task does not wait for it.
  */
 export function withoutOwnPlaces(source: ViewSource, places: OwnPlaces, isConnected: () => boolean): ViewSource {
   return {

@@ -13,7 +13,7 @@ import { requireReadable } from '../common/job-read-access.ts';
 import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { fetchDeferredResults } from './copies/fetch-deferred-results.ts';
-import { changeFolder, type ChangeRequestInput } from './results/change-requests.ts';
+import { handleChangeRequest, type ChangeRequestInput } from './results/change-requests.ts';
 import type { ChangesWithoutSwarm } from './results/changes-without-swarm.ts';
 import type { ChangeAction } from './results/folder-changes.ts';
 import type { JobInfo } from './results/records/job-info.ts';
@@ -53,7 +53,9 @@ export function createResultsService(
 ): SkeinServices['results'] {
   const change = (action: ChangeAction) => (request: ChangeRequestInput) => {
     requireAbsolute(request.cwd);
-    return holder.current === null ? withoutSwarm.run(action, request) : changeFolder(holder.current, action, request);
+    return holder.current === null
+      ? withoutSwarm.run(action, request)
+      : handleChangeRequest(holder.current, action, request);
   };
   return {
     list: async ({ selector, from }) => {

@@ -1,6 +1,9 @@
 /**
  * The work of `skein undo`: restores a folder to its state before a job, and leaves alone any file that the user has changed since.
  * Every step is decided from what is on the disk now, so running it again after a crash finishes the work.
+ *
+ * `run.history` comes from the job's change log. `writer/folder-writer.ts` adds to that log and copies each old version as it delivers
+ * results, and it carries out the steps that are decided here too.
  */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
@@ -25,13 +28,13 @@ export async function undoChanges(run: ChangeRun): Promise<void> {
     if (!run.isPreview) await succeeds(run.log.add([{ kind: 'undo', state }]));
   };
   await logState('started');
-  await run.untilSettled(() => undoOnce(run));
+  await run.untilSettled(() => undoPass(run));
   // Finder and Explorer rewrite their own files all the time, so those are not worth reporting.
   run.report.forget(new Set(run.report.left.map(({ name }) => name).filter(isSystemFile)));
   await logState(run.report.left.length > 0 ? 'unfinished' : 'ended');
 }
 
-async function undoOnce(run: ChangeRun): Promise<void> {
+async function undoPass(run: ChangeRun): Promise<void> {
   const { formerNames, isSettled } = await setSuccessorsAside(run);
   const merged = await mergedSpellings(run);
   const mergedNames = new Set(merged.flatMap(({ from, to }) => [from, to]));
@@ -43,20 +46,29 @@ async function undoOnce(run: ChangeRun): Promise<void> {
   const wasFolder = ({ original }: PathHistory): boolean => original?.type === 'folder';
   const folderPaths = paths.filter(([, path]) => wasFolder(path));
   const restoredFolders = await run.takeSteps(await restoringSteps(run, folderPaths));
-  const settled = await moveBack(run, paths);
+  const handledByMoves = await moveBack(run, paths);
 
-  const otherPaths = paths.filter(([name, path]) => !wasFolder(path) && !settled.has(name));
-  // An earlier undo may have given the job's version another time.
-  const jobsTimesOf = (name: string): readonly number[] =>
-    (run.history.paths.get(name)?.results ?? []).flatMap((result) =>
-      result?.type === 'file' ? (result.modifiedMs ?? []) : [],
-    );
-  const steps = await withSourceTimes(run, await restoringSteps(run, otherPaths), jobsTimesOf);
+  const otherPaths = paths.filter(([name, path]) => !wasFolder(path) && !handledByMoves.has(name));
+  const steps = await withSourceTimes(run, await restoringSteps(run, otherPaths), (name) => resultTimesOf(run, name));
   await run.takeSteps(steps.filter(({ type }) => type !== 'delete'));
   const respelled = [...run.history.respellings].reverse().map(([name, spelling]) => ({ from: spelling, to: name }));
   await respellAll(run, [...respelled, ...merged]);
 
   // Results are removed last, when it is known whether the files that they were made from are back.
+  await removeResults(run, steps);
+  await finishFolders(run, restoredFolders);
+  run.report.rename((name) => formerNames.get(name) ?? name);
+  for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
+}
+
+/** The modification times that the job's versions of a file have had. An earlier undo may have given such a version another time. */
+const resultTimesOf = (run: ChangeRun, name: string): readonly number[] =>
+  (run.history.paths.get(name)?.results ?? []).flatMap((result) =>
+    result?.type === 'file' ? (result.modifiedMs ?? []) : [],
+  );
+
+/** Takes the deletions among `steps`: first those of files, and then those of the folders that are empty. */
+async function removeResults(run: ChangeRun, steps: readonly Step[]): Promise<void> {
   const removals = steps.filter((step) => step.type === 'delete');
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
   const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
@@ -65,9 +77,6 @@ async function undoOnce(run: ChangeRun): Promise<void> {
     run,
     removedFolders.map(({ name }) => ({ name, line: undoLine })),
   );
-  await finishFolders(run, restoredFolders);
-  run.report.rename((name) => formerNames.get(name) ?? name);
-  for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
 }
 
 /**

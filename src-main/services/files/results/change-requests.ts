@@ -23,15 +23,15 @@ export interface ChangeRequestInput {
   readonly force?: boolean | undefined;
 }
 
-interface ChangeFolderDependencies extends JobResultsDependencies {
+interface ChangeRequestDependencies extends JobResultsDependencies {
   readonly membership: MembershipSet;
   readonly clock: Clock;
 }
 
 const undoMs = undoDays * 24 * 3_600_000;
 
-export async function changeFolder(
-  { self, replica, delivery, membership, submissions, clock }: ChangeFolderDependencies,
+export async function handleChangeRequest(
+  { self, replica, delivery, membership, submissions, clock }: ChangeRequestDependencies,
   action: ChangeAction,
   request: ChangeRequestInput,
 ): Promise<Unrendered<ChangeReportView>> {

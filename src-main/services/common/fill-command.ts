@@ -4,6 +4,7 @@ import { cmdCommandIndex, isPlainForCmd, joinCmdCommand } from '../../windows/cm
 import { CommandValues, valueMark, type CommandValue } from './command-values.ts';
 import { quoteForPosix } from './posix-quoting.ts';
 import { quoteForPowerShell } from './powershell-quoting.ts';
+import { quoteForPython } from './python-quoting.ts';
 import { shellScriptsIn } from './shell-scripts.ts';
 
 /** Returns a command's arguments with each value replaced by the result of `mark`. */
@@ -16,8 +17,8 @@ type Template = (mark: (value: CommandValue) => string) => readonly string[];
 export type CmdJoining = 'always' | 'if-needed' | 'never';
 
 /**
- * Substitutes values into a command so that each arrives as literal text: inside a shell script, a value is quoted for
- * its syntactic context. Throws `bad-input` for a value that cannot be made safe.
+ * Substitutes values into a command so that each arrives as literal text: inside a shell script or a Python string,
+ * a value is quoted for its syntactic context. Throws `bad-input` for a value that cannot be made safe.
  */
 export function fillCommand(template: Template, joinsCmd: CmdJoining): readonly string[] {
   const values = new CommandValues();
@@ -42,6 +43,7 @@ export function fillCommand(template: Template, joinsCmd: CmdJoining): readonly 
 }
 
 function quoteScripts(argv: readonly string[], values: CommandValues): void {
+  quoteForPython(argv, values);
   for (const { language, from, to } of shellScriptsIn(argv)) quoteScript(language, argv.slice(from, to), values);
 }
 

@@ -25,8 +25,10 @@ export const programName = (word: string): string =>
 
 export const isPosixShell = (program: string): boolean => posixShell.test(programName(program));
 
+export const takesOnlyText = (argv: readonly string[]): boolean => textPrograms.test(programName(argv[0] ?? ''));
+
 export function shellScriptsIn(argv: readonly string[]): readonly ShellScript[] {
-  if (textPrograms.test(programName(argv[0] ?? ''))) return [];
+  if (takesOnlyText(argv)) return [];
   const scripts: ShellScript[] = [];
   for (let at = 0; at < argv.length; at++) {
     const script = scriptOf(argv, at);

@@ -187,13 +187,15 @@ describe('text', () => {
     expect(await sh(script)).toBe('key\na\nb\nc');
   });
 
-  it('passes through a pipe in order, which reports failed blocks and stops with its reader', async () => {
+  it('passes through a pipe in order, which stops at a failed block or with its reader', async () => {
     const { sh } = await folder();
     expect(await sh('seq 1000000 | skein split --pipe --by 500K -- sed s/1/x/ | cksum')).toBe(
       await sh('seq 1000000 | sed s/1/x/ | cksum'),
     );
     expect(await sh('seq 3 | skein split --pipe --by 1lines -- grep -v 2')).toBe('1\n3');
-    expect(await sh("seq 3 | skein split --pipe --by 1lines -- awk '/2/ { exit 1 } 1' || echo $?")).toBe('1\n3\n10');
+    expect(await sh("seq 3 | skein split --pipe --by 1lines -- awk '/2/ { exit 1 } 1' || echo $?")).toBe('1\n10');
+    const endless = "seq inf | skein split --pipe --by 1lines -- awk '/2/ { exit 1 } 1' 2>&1 || echo $?";
+    expect(await sh(endless)).toMatch(/^1\nskein: block-2 failed, so the output ends before it .*\n10$/m);
     expect(await sh('yes | TMPDIR=$PWD skein split --pipe --by 1M -- cat | head -1 || ls -d skein-pipe* || true')).toBe(
       'y',
     );

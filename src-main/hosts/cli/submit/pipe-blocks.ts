@@ -37,7 +37,7 @@ const cancelTimeoutMs = 15_000;
 
 /**
  * Runs a job for each block of standard input and writes their output in order. Blocks wait in temporary files, and input is
- * read only as fast as output is taken. As in GNU Parallel, a failed block does not stop the others.
+ * read only as fast as output is taken. A failed block ends the output, so that it never has a gap.
  */
 export async function runPipe(
   context: CliContext,
@@ -203,11 +203,9 @@ class Pipe {
     await printTaskOutput(context, detail.tasks, ['stderr']);
     const code = outcomeExitCode(detail, false);
     if (code !== exitCodes.done) {
-      this.exitCode = code;
-      await removeFile(block);
-      return context.note(
-        `skein: the output of ${basename(block)} is missing (job ${job}: ${detail.job.delivery?.error || detail.job.reason})`,
-      );
+      const reason = detail.job.delivery?.error || detail.job.reason;
+      context.note(`skein: ${basename(block)} failed, so the output ends before it (job ${job}: ${reason})`);
+      return this.stop(code);
     }
     const start = this.#hasHeader ? await this.#repeatedHeaderBytes(block, result) : 0;
     let last: Buffer | undefined;

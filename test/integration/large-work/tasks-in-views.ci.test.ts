@@ -258,7 +258,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const out = temporary.path;
     const { sh } = await folder({
       'job.sh': `mkdir -p ${out}/deep ${out}/empty /tmp/hsperfdata_ada; echo $2 > ${out}/deep/$1
-        touch ${out}/.lock /tmp/.lock /tmp/hsperfdata_ada/1 ${out}-$1`,
+        mkdir -p ${out}/.meta; echo $2 > ${out}/.meta/$1; touch ${out}/.lock /tmp/.lock /tmp/hsperfdata_ada/1 ${out}-$1`,
     });
     expect(await sh('skein run --on bob -- sh job.sh a 0 2>&1 || echo "code $?"')).toMatch(/answers --send.*code 2$/s);
     await sh(`skein answers --send ${out}`);
@@ -270,7 +270,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
         .match(/\/tmp\/[\w.-]*\w/g)
         ?.sort(),
     ).toEqual([`${out}-a`, `${out}-b`]);
-    expect(await sh(`cd ${out}; ls -A; cat deep/a deep/b`)).toBe('deep\n1\n1');
+    expect(await sh(`cd ${out}; ls -A; cat deep/a deep/b .meta/a`)).toBe('.lock\n.meta\ndeep\n1\n1\n1');
     await sh('skein submit --wait --on bob --each n=a,b -- sh job.sh {n} 2');
     expect(await sh(`cat ${out}/deep/*; skein undo last --yes >&2; cat ${out}/deep/*`)).toBe('2\n2\n1\n1');
     await sh(`echo 'mkdir -p ${out}/deep; echo 3 >> ${out}/deep/a' > job.sh; ! skein run --on bob -- sh job.sh`);

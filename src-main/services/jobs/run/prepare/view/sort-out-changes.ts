@@ -24,8 +24,8 @@ interface Rules {
   readonly isSingleTask: boolean;
 }
 
-/** Hidden entries, and the folder that Java keeps in `/tmp` whatever `TMPDIR` says. */
-const litter = /\/\.|^tmp\/hsperfdata_/;
+/** Hidden entries at the top of `/tmp`, and the folder that Java keeps there whatever `TMPDIR` says. */
+const litter = /^tmp\/(\.|hsperfdata_)/;
 
 export function sortOutChanges(
   changes: readonly ViewChange[],
